@@ -235,10 +235,14 @@ class Kubelets:
                 self.plane.request("DELETE", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": metadata["uid"]}})
             return
         is_real = pod["spec"]["containers"][0]["image"] == IMAGE
+        ready = {"type": "Ready", "status": "True", "lastTransitionTime": timestamp()}
+        conditions = {entry["type"]: entry["status"] for entry in pod["status"].get("conditions", [])}
+        # The control plane has marked the pods of a node that was silent.
+        if is_real and conditions.get("Ready") == "False":
+            pod |= self.plane.request("PATCH", f"{path}/status", {"status": {"conditions": [ready]}})
         if pod["status"]["phase"] == "Pending":
             if not self.mount(pod):
                 return
-            ready = {"type": "Ready", "status": "True", "lastTransitionTime": timestamp()}
             status: Json = {"phase": "Running", "conditions": [ready]}
             if is_real:
                 status["podIP"] = str(next(self.addresses))

@@ -131,7 +131,7 @@ class Rack(Kubelets):
         # Each start of a writer as (volume, node, the other nodes that were writing to it).
         self.starts: list[tuple[str, str, list[str]]] = []
         super().__init__(plane, names, cleanup)
-        run("ip", "route", "add", "10.76.0.0/24", "dev", "lab")
+        run("ip", "route", "replace", "10.76.0.0/24", "dev", "lab")
         driver = {"metadata": {"name": DRIVER}, "spec": {"attachRequired": True}}
         plane.request("POST", "/apis/storage.k8s.io/v1/csidrivers", driver)
         with ThreadPoolExecutor(4) as pool:
@@ -140,6 +140,9 @@ class Rack(Kubelets):
         managed = {"metadata": {"annotations": {"volumes.kubernetes.io/controller-managed-attach-detach": "true"}}}
         for index, (name, machine) in enumerate(self.machines.items()):
             plane.request("PATCH", f"/api/v1/nodes/{name}", managed)
+            # The next module's rack has the same addresses.
+            cleanup.callback(machine.stop_listening)
+            cleanup.callback(machine.cut_off)
             machine.report()
             plane.request("POST", LEASES, {"metadata": {"name": name}} | renewal())
             threading.Thread(target=machine.renew, args=(10 * index / len(names),), daemon=True).start()
