@@ -26,6 +26,8 @@ import Testing
         for (question, counts) in zip(GateQuestion.allCases, report.coverage.gate) {
             // The simulated cluster has no guests; the scenarios vm-* ask these.
             if [.targetReady, .migrationSafe, .outsideGuestsSafe].contains(question) { continue }
+            // Nor has it disks; HangGateTests and the drills in test_slow_storage.py ask these.
+            if [.storageResponds, .peerConsents].contains(question) { continue }
             // Said only where it is no.
             let place = question == .causeStands ? 1 : 0
             #expect(counts[place] > 0, "\(question.rawValue) was never answered")
