@@ -51,6 +51,31 @@ import Testing
         #expect(!assessment.findings.isEmpty && !assessment.stalls)
     }
 
+    private func hung(_ drive: Measurement) -> MeasurementBench {
+        var bench = MeasurementBench()
+        bench.find(drive, MeasurementBench.drive("sdb"))
+        bench.use("sda", [Self.root])
+        bench.uses["sda"]?.requests = RequestTimes(stalledSeconds: 80, typicalMilliseconds: 0, bestMilliseconds: 0)
+        bench.passes(3)
+        return bench
+    }
+
+    @Test func theCountersEndTheHangOfAVolumeWithoutHealthData() throws {
+        var bench = hung(MeasurementBench.drive("sda", [], condition: .unsupported))
+        let finding = try #require(bench.assessment.stall)
+        #expect(bench.assessor.evidence(at: bench.clock.now).state(of: finding, FaultyPart()) == .standing)
+        bench.uses["sda"]?.requests = nil
+        bench.pass()
+        #expect(bench.assessor.evidence(at: bench.clock.now).state(of: finding, FaultyPart()) == .good)
+    }
+
+    @Test func aDriveThatWasPulledNoLongerStalls() throws {
+        var bench = hung(MeasurementBench.drive("sda"))
+        try #require(bench.assessment.stalls)
+        (bench.found["sda"], bench.uses["sda"]) = (nil, nil)
+        #expect(!bench.passes(3).stalls)
+    }
+
     @Test func theWatchedDrivesAreThoseWhoseHangMakesItRed() {
         var bench = MeasurementBench()
         for (name, carries) in ["sda": Self.mirror(), "sdb": Self.mirror(), "sdc": [], "sdd": [Self.root]] {

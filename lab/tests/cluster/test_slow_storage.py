@@ -26,7 +26,8 @@ EVERYTHING = (
 # The daemon names the needed drives twice a minute, after the probe's second pass.
 UNTIL_WATCHED = 45
 
-pytestmark = [pytest.mark.slow, pytest.mark.spoils_lab]
+# One at a time: mkfs looks at every loop device, and would wait for the hung one of another lab.
+pytestmark = [pytest.mark.slow, pytest.mark.spoils_lab, pytest.mark.xdist_group("heavy")]
 
 
 @pytest.fixture(autouse=True)
@@ -151,7 +152,6 @@ def test_standby_disk_hangs(drill: Drill, disks: contextlib.ExitStack) -> None:
 
 
 @pytest.mark.seconds(240)
-@pytest.mark.xdist_group("heavy")
 @pytest.mark.parametrize("what", ["data", "everything", "everything-on-dc"])
 def test_pg_hangs(drill: Drill, disks: contextlib.ExitStack, what: str) -> None:
     source, target = profile.PAIR
@@ -166,7 +166,6 @@ def test_pg_hangs(drill: Drill, disks: contextlib.ExitStack, what: str) -> None:
 
 
 @pytest.mark.seconds(280)
-@pytest.mark.xdist_group("heavy")
 @pytest.mark.parametrize("what", ["data", "everything"])
 def test_pg_standby_hangs(drill: Drill, disks: contextlib.ExitStack, what: str) -> None:
     """The primary goes on alone. The standby is powered off only if its Pacemaker hangs too."""
@@ -190,7 +189,6 @@ def test_pg_standby_hangs(drill: Drill, disks: contextlib.ExitStack, what: str) 
 
 
 @pytest.mark.seconds(300)
-@pytest.mark.xdist_group("heavy")
 @pytest.mark.parametrize("case", ["both", "after-standby"])
 def test_pg_hang_is_left(drill: Drill, disks: contextlib.ExitStack, case: str) -> None:
     """Both disks hang, or the standby was dropped just before. A power-off would not help."""
@@ -224,7 +222,6 @@ def test_pg_hang_is_left(drill: Drill, disks: contextlib.ExitStack, case: str) -
 
 
 @pytest.mark.seconds(240)
-@pytest.mark.xdist_group("heavy")
 def test_vm_disk_hangs(drill: Drill, disks: contextlib.ExitStack) -> None:
     source = drill.active()
     target = profile.other(source)

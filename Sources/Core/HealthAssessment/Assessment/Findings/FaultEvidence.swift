@@ -119,11 +119,13 @@ package struct FaultEvidence {
         let component: Component = finding.component
         if finding.rule == TestFault.rule { return .good }
         if finding.isAboutWholeProbe { return state(ofProbeIn: finding) }
-        // A drive that stalls answers no probe either.
+        // The kernel's counters tell, also of a volume that gives no health data.
         if RequestRules.all.contains(where: { $0.id == finding.rule }), freshness.isFresh(KnownDrive.probe),
-            measurements[KnownDrive.probe].uses[ComponentKey(component)]?.use.requests != nil
+            case let disks = measurements[KnownDrive.probe],
+            let use: DeviceUse = disks.uses[ComponentKey(component)]?.use,
+            disks.record(of: ComponentKey(component))?.missed ?? 0 == 0
         {
-            return .standing
+            return use.requests == nil ? .good : .standing
         }
         let key: SensorKey = SensorKey(probe: "bmc", component: component)
         let isLogged: Bool? = eventLog.isAsserted[finding.id]

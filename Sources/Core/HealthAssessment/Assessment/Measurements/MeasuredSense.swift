@@ -30,7 +30,11 @@ struct MeasuredSense: Sendable {
 
     mutating func recordUses(in pass: ProbePass) {
         // What depended on a missing part still determines the impact of its loss.
-        if pass.isInventory { uses = uses.filter { isMissing($0.key) }.mapValues { ($0.use, pass.instant) } }
+        if pass.isInventory {
+            uses = uses.filter { isMissing($0.key) }.mapValues { ($0.use, pass.instant) }
+            // Its requests have ended with it.
+            for key in uses.keys { uses[key]?.use.requests = nil }
+        }
         for case .use(let use) in pass.readings where uses.count < Self.limit {
             let key = ComponentKey(use.component)
             if let known = uses[key], known.at == pass.instant, !isMissing(key) {
