@@ -26,6 +26,7 @@ def migration_gap(machine: vm.Machine) -> int:
     target, began = profile.other(machine.host), boottime()
     resources.command("crm_resource", "--move", "--resource", vm.NAME, "--node", target)
     machine.wait_on(target)
+    resources.command("crm_resource", "--clear", "--resource", vm.NAME)
     return machine.client.gap_ms(began)
 
 

@@ -21,7 +21,7 @@ class BMC:
         self.directory = directory
         # Not a loopback address, so that a guest's pods reach it too.
         self.address = f"10.75.0.{number}"
-        run("ip", "address", "add", f"{self.address}/32", "dev", "lo")
+        run("ip", "address", "replace", f"{self.address}/32", "dev", "lo")
         generator = [sys.executable, str(ROOT / "lab/bmc/generate.py"), str(directory), "bmc", self.address, "623"]
         subprocess.check_call([*generator, str(CONSOLE_PORT)], env=os.environ | {"POLL": "600000"})
         shutil.copy(ROOT / "lab/bmc/test-chassis.sh", directory / "chassis.sh")
