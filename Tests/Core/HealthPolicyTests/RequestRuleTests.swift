@@ -53,7 +53,7 @@ import Testing
 
     private func hung(_ drive: Measurement) -> MeasurementBench {
         var bench = MeasurementBench()
-        bench.find(drive, MeasurementBench.drive("sdb"))
+        bench.find(drive, MeasurementBench.drive("sdb", [], condition: .unsupported))
         bench.use("sda", [Self.root])
         bench.uses["sda"]?.requests = RequestTimes(stalledSeconds: 80, typicalMilliseconds: 0, bestMilliseconds: 0)
         bench.passes(3)

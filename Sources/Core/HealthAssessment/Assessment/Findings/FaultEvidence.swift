@@ -119,13 +119,13 @@ package struct FaultEvidence {
         let component: Component = finding.component
         if finding.rule == TestFault.rule { return .good }
         if finding.isAboutWholeProbe { return state(ofProbeIn: finding) }
-        // The kernel's counters tell, also of a volume that gives no health data.
-        if RequestRules.all.contains(where: { $0.id == finding.rule }), freshness.isFresh(KnownDrive.probe),
-            case let disks = measurements[KnownDrive.probe],
-            let use: DeviceUse = disks.uses[ComponentKey(component)]?.use,
+        // The kernel's counters tell, also where no drive gives health data, and the probe therefore is never fresh.
+        if RequestRules.all.contains(where: { $0.id == finding.rule }),
+            case let disks = measurements[KnownDrive.probe], let known = disks.uses[ComponentKey(component)],
+            known.at.age(at: freshness.now) <= freshness.measurementLimit(of: KnownDrive.probe),
             disks.record(of: ComponentKey(component))?.missed ?? 0 == 0
         {
-            return use.requests == nil ? .good : .standing
+            return known.use.requests == nil ? .good : .standing
         }
         let key: SensorKey = SensorKey(probe: "bmc", component: component)
         let isLogged: Bool? = eventLog.isAsserted[finding.id]
