@@ -86,17 +86,22 @@ class SlowDisk:
 @contextlib.contextmanager
 def attached() -> Iterator[SlowDisk]:
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
-        image, export, control = (Path(folder, name) for name in ("image", "export", "control"))
+        image, export, control, nbd = (Path(folder, name) for name in ("image", "export", "control", "nbd"))
         export.touch()
-        # Not through the daemon, on whose export mkfs leaves a corrupt journal.
         run(["mkfs.ext4", "-q", "-E", "lazy_itable_init=0", image, "1G"])
         options = f"""--object throttle-group,id=limit --blockdev file,node-name=image,filename={image}
             --blockdev throttle,node-name=slow,file=image,throttle-group=limit
-            --export fuse,id=export,node-name=slow,mountpoint={export},writable=on,allow-other=off
+            --nbd-server addr.type=unix,addr.path={nbd} --export nbd,id=export,node-name=slow,name=disk,writable=on
             --chardev socket,id=control,path={control},server=on,wait=off --monitor chardev=control"""
         server = stack.enter_context(subprocess.Popen(["qemu-storage-daemon", *options.split()]))
         stack.callback(server.terminate)
-        wait_for("the image to be served", lambda: control.exists() and export.stat().st_size > 0, 30)
+        wait_for("the storage daemon", control.exists, 30)
+        # The daemon's own FUSE export corrupts a file system.
+        bridge = stack.enter_context(subprocess.Popen(["nbdfuse", export, f"nbd+unix:///disk?socket={nbd}"]))
+        # Another lab's node may have inherited the mount.
+        stack.callback(bridge.kill)
+        stack.callback(run, ["umount", "--lazy", export], check=False)
+        wait_for("the image to be served", lambda: export.stat().st_size > 0, 30)
         device: str = run(["losetup", "--find", "--show", "--direct-io=on", export]).stdout.strip()
         stack.callback(run, ["losetup", "--detach", device])
         yield SlowDisk(device, server, control)
