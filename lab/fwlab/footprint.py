@@ -24,6 +24,7 @@ def measure(seconds):
         wait_for("the exporter's sensors", lambda: "CPU Temp" in tunnel.get(NODE, "/metrics", IPMI_PORT), 120, 1)
         scrape_for(SETTLE)
         groups["forewarn"] = ours(extensions=False) + nodes.processes(NODE, monitor.NAME)
+        groups["forewarn"] += nodes.processes(NODE, "forewarn-stall")
         first = {pid: sample(pid) for pids in groups.values() for pid in pids}
         fencer, agents = fence_agents()
         asked = {"forewarn": len(reference.requests("forewarn")), "exporters": len(reference.requests("exporter"))}
