@@ -12,7 +12,10 @@ protocol StallLink: Sendable {
     func send(_ message: StallMessage)
 }
 
-/// Through Corosync. Its library blocks while Corosync hangs, so all state belongs to one queue.
+/// Through Corosync. Its library blocks while Corosync hangs, so it is called on a queue of its own.
+///
+/// It is safe to share: `group` and `source` are private, and only blocks on the serial `queue` touch them. Those are the
+/// bodies of `connect` and `send`, and the two handlers of the source, which targets that queue.
 final class CorosyncStallLink: StallLink, @unchecked Sendable {
     private let queue: DispatchQueue = DispatchQueue(label: "forewarn.stalls")
     private var group: ProcessGroup?
