@@ -91,10 +91,10 @@ fi
 
 %preun
 if [ "$1" = 0 ]; then
-    # Pacemaker could no longer stop such a database, and would fence this node.
+    # Pacemaker could no longer stop such a resource, and would fence this node.
     if cibadmin --query --scope resources 2>/dev/null | grep '<primitive ' | grep 'provider="forewarn"' |
-        grep -Eq 'type="(pgsql|pgsqlms|mysql|redis|valkey)"'; then
-        echo "A database runs under Forewarn's resource agent. Run forewarn protect database NAME --undo first." >&2
+        grep -Eq 'type="(pgsql|pgsqlms|mysql|redis|valkey|VirtualDomain)"'; then
+        echo "A database or guest runs under Forewarn's resource agent. Run forewarn protect database NAME --undo, or forewarn protect vm NAME --undo, first." >&2
         exit 1
     fi
     if [ -d /run/systemd/system ]; then

@@ -7,7 +7,7 @@
      Keep comments up here: crmsh cannot read a configuration that contains them. -->
 <configuration>
   <resources>
-    <primitive id="vm1" class="ocf" provider="heartbeat" type="VirtualDomain">
+    <primitive id="vm1" class="ocf" provider="forewarn" type="VirtualDomain">
       <instance_attributes id="vm1-parameters">
         <nvpair id="vm1-config" name="config" value="/etc/libvirt/vm1.xml"/>
         <nvpair id="vm1-hypervisor" name="hypervisor" value="qemu:///system"/>

@@ -2,6 +2,7 @@
 """Seconds from a fault until the peer serves, with Corosync's default timeouts.
 
 link    a dead service link, against ocf:heartbeat:ethmonitor without Forewarn
+uplink  the dead uplink of a guest's bridge, against the same
 hang    a hung disk under PostgreSQL, against ocf:heartbeat:storage-mon with Forewarn in shadow mode
 
 Each measurement gets a new lab. A missed target is printed, and does not change the exit code.
@@ -25,12 +26,13 @@ from fwlab import node as nodes  # noqa: E402
 from fwlab.drill import Drill  # noqa: E402
 from fwlab.shell import LabError, say  # noqa: E402
 from fwlab.topology import Topology  # noqa: E402
-from fwlab.workloads import postgresql, resources  # noqa: E402
+from fwlab.workloads import hypervisor, postgresql, resources, vm  # noqa: E402
 
 TIMEOUT: int = 180
 # For each part: the measurement, its baseline, and the target for their ratio.
 RATIOS: dict[str, list[tuple[str, str, float]]] = {
     "link": [("dead link", "ethmonitor", 0.5)],
+    "uplink": [("dead uplink", "ethmonitor under a guest", 0.2)],
     "hang": [("hung disk", "storage-mon", 0.35)],
 }
 # The agent's default parameters, and the operations that its metadata advises.
@@ -82,15 +84,39 @@ def dead_link(build: Path) -> float:
         return cut_link(drill)
 
 
-def ethmonitor(build: Path) -> float:
+def watch_by_ethmonitor(drill: Drill, link: str, resource: str) -> None:
     def links_are_up() -> bool:
-        return all(cluster.attribute(node, "ethmonitor-eth0") == "1" for node in profile.PAIR)
+        return all(cluster.attribute(node, f"ethmonitor-{link}") == "1" for node in profile.PAIR)
 
+    resources.command("cibadmin", "--create", "--scope", "resources", "--xml-text", ETHMONITOR.replace("eth0", link))
+    drill.until("ethmonitor to report both links", links_are_up, TIMEOUT, 0.5)
+    rule = NEEDS_LINK.replace("eth0", link).replace('"svc"', f'"{resource}"')
+    resources.command("cibadmin", "--create", "--scope", "constraints", "--xml-text", rule)
+
+
+def ethmonitor(build: Path) -> float:
     with pair(build, agents=False) as drill:
-        resources.command("cibadmin", "--create", "--scope", "resources", "--xml-text", ETHMONITOR)
-        drill.until("ethmonitor to report both links", links_are_up, TIMEOUT, 0.5)
-        resources.command("cibadmin", "--create", "--scope", "constraints", "--xml-text", NEEDS_LINK)
+        watch_by_ethmonitor(drill, "eth0", "svc")
         return cut_link(drill)
+
+
+def dead_uplink(build: Path, acts: bool) -> float:
+    source, target = profile.PAIR
+    with pair(build) as drill:
+        health.bring_about(True, TIMEOUT)
+        with vm.running(source) as machine:
+            if acts:
+                hypervisor.watch_uplinks()
+                drill.until("both uplinks to count as working", cluster.links_work, TIMEOUT, 0.5)
+            else:
+                watch_by_ethmonitor(drill, "eth3", vm.NAME)
+            time.sleep(random.uniform(30, 40))
+            drill.inject(f"the guests' uplink on {source} loses its carrier")
+            hypervisor.set_uplink(source, "down")
+            arrival = machine.wait_on(target)
+            machine.check_uninterrupted(source, target)
+            # The client's own connection waits for its next retransmission.
+            return float(arrival - drill.t0) / 1e9
 
 
 def watch_by_storage_mon(device: str) -> None:
@@ -137,6 +163,8 @@ def compare(build: Path, parts: list[str], runs: int) -> None:
     measurements: dict[str, Callable[[], float]] = {
         "dead link": lambda: dead_link(build),
         "ethmonitor": lambda: ethmonitor(build),
+        "dead uplink": lambda: dead_uplink(build, acts=True),
+        "ethmonitor under a guest": lambda: dead_uplink(build, acts=False),
         "hung disk": lambda: hung_disk(build, acts=True),
         "storage-mon": lambda: hung_disk(build, acts=False),
     }

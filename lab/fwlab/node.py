@@ -187,6 +187,9 @@ def database_agents(agents: pathlib.Path) -> None:
     """Forewarn's resource agents and its alert. The stock agents stay as Debian ships them."""
     for name in ("pgsql-lag", "replica-lag", "relay-log"):
         install(profile.EXAMPLES / name, agents / "forewarn" / name)
+    # Earlier releases have none.
+    if (profile.EXAMPLES / "VirtualDomain").exists():
+        install(profile.EXAMPLES / "VirtualDomain", agents / "forewarn/VirtualDomain")
     (agents.parents[1] / "forewarn").mkdir(exist_ok=True)
     install(profile.EXAMPLES / "promotion-alert", agents.parents[1] / "forewarn/promotion-alert")
     for name in ("pgsql", "pgsqlms", "mysql", "redis", "valkey"):

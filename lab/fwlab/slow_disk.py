@@ -71,6 +71,16 @@ class SlowDisk:
                     raise OSError(f"the storage daemon answers {answer}")
 
     @contextlib.contextmanager
+    def read(self) -> Iterator[None]:
+        """From its start, as a backup would. The reader ends by itself once the disk answers."""
+        argv = ["dd", f"if={self.device}", "of=/dev/null", "bs=64k", "iflag=direct"]
+        reader = subprocess.Popen(argv, stderr=subprocess.DEVNULL)
+        try:
+            yield
+        finally:
+            reader.terminate()
+
+    @contextlib.contextmanager
     def written(self, writers: int = 1) -> Iterator[None]:
         """Each writer has its own part of the disk, so that their requests are not merged."""
         loop = 'trap exit TERM; while :; do dd if=/dev/zero of="$0" bs=4k count=20 seek="$1" oflag=direct; done'
@@ -88,7 +98,9 @@ def attached() -> Iterator[SlowDisk]:
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
         image, export, control, nbd = (Path(folder, name) for name in ("image", "export", "control", "nbd"))
         export.touch()
-        run(["mkfs.ext4", "-q", "-E", "lazy_itable_init=0", image, "1G"])
+        # With /proc, mkfs looks at every mounted device, and would wait for the hung one of another lab.
+        script = 'mount -t tmpfs none /proc && EXT2FS_NO_MTAB_OK=1 mkfs.ext4 -q -E lazy_itable_init=0 "$0" 1G'
+        run(["unshare", "--mount", "sh", "-c", script, image])
         options = f"""--object throttle-group,id=limit --blockdev file,node-name=image,filename={image}
             --blockdev throttle,node-name=slow,file=image,throttle-group=limit
             --nbd-server addr.type=unix,addr.path={nbd} --export nbd,id=export,node-name=slow,name=disk,writable=on

@@ -7,10 +7,12 @@ import os
 import re
 import subprocess
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from apply_profile import set_value
+from fwlab import slow_disk
 from profile_server import CONFIGURATION, Server
 from profiles import MEMORY, PROFILES
 
@@ -73,6 +75,28 @@ class Hardware:
         )
         line = "NVRM: Xid (PCI:0000:3b:00): 79, pid=0, GPU has fallen off the bus."
         log.write_text(f"3,0,{time.monotonic_ns() // 1000},-;{line}\n")
+
+    @contextlib.contextmanager
+    def slow_drive(self) -> Iterator[slow_disk.SlowDisk]:
+        """Starts the disk probe, which watches a drive that has a writer."""
+        settings = self.directory / "forewarn.toml"
+        earlier = settings.read_text()
+        with slow_disk.attached() as disk, disk.written(4):
+            text = earlier.replace("[access]\n", '[access]\ndisk_user = "root"\n')
+            settings.write_text(f'{text}[disk]\nalso = ["{disk.name}"]\n')
+            self.stop_daemon()
+            self.start_daemon()
+            self.server.spawn(BUILD / "forewarn-probe", "disk", "--config", settings)
+            probe = self.server.processes[-1]
+            time.sleep(15)
+            try:
+                yield disk
+            finally:
+                probe.kill()
+                self.server.processes.remove(probe)
+                settings.write_text(earlier)
+                self.stop_daemon()
+                self.start_daemon()
 
     def set_mode(self, mode: str) -> None:
         settings = self.directory / "forewarn.toml"

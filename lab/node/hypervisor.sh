@@ -18,7 +18,6 @@ libvirtd)
     cat >/etc/libvirt/libvirtd.conf <<CONF
 listen_tls = 0
 listen_tcp = 1
-listen_addr = "10.61.0.$index"
 auth_tcp = "none"
 auth_unix_ro = "none"
 auth_unix_rw = "none"

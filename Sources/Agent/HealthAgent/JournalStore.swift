@@ -43,7 +43,7 @@ package struct JournalStore: JournalPort {
 
     /// Details stay as they are kept: `unfolded` makes lists and objects of them again.
     package func eachEntry(_ body: (JournalDocument) -> Void) async throws {
-        journal.eachRecord { record in
+        await journal.eachRecord { record in
             body(
                 JournalDocument(
                     wallTime: record.wall, monotonicMilliseconds: record.at.nanoseconds / 1_000_000, kind: record.kind,

@@ -62,9 +62,13 @@ package final class Journal: Sendable {
 
     /// Every record that there is, oldest first and one at a time: those of the files, and the newest ones of which the
     /// disk has not heard yet. Lines that are no records are left out. For a person's question, never for a decision.
-    package func eachRecord(_ body: (JournalRecord) -> Void) {
+    /// There are none if the disk does not answer within `patience`.
+    package func eachRecord(patience: Duration = .seconds(3), _ body: (JournalRecord) -> Void) async {
         let newest = memory.withLock(\.records)
-        let lines = file.withLock { $0.lines() }
+        let (answers, answer) = AsyncStream<[ArraySlice<UInt8>]>.makeStream()
+        queue.async { [self] in answer.yield(file.withLock { $0.lines() }) }
+        DispatchQueue.global().asyncAfter(deadline: .now() + patience / .seconds(1)) { answer.finish() }
+        guard let lines: [ArraySlice<UInt8>] = await answers.first(where: { _ in true }) else { return }
         let decoder = JSONDecoder()
         var last: JournalRecord?
         for line in lines {

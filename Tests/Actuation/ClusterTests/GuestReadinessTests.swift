@@ -29,6 +29,21 @@ import Testing
         #expect(await pair.verdict() == "ready")
     }
 
+    @Test func bothNodesKnowTheLinksOfTheClustersGuestsAlone() async throws {
+        let own =
+            "<interface type='bridge'><source bridge='br0'/></interface>"
+            + "<interface type='direct'><source dev='eth4' mode='bridge'/></interface>"
+            + "<interface type='bridge'><source bridge='br1'/><link state='down'/></interface>"
+        let other = GuestPair.domain("other", devices: "<interface type='bridge'><source bridge='br2'/></interface>")
+        let pair = try await GuestPair(domains: GuestPair.domain(devices: own) + other)
+        await pair.run()
+        for node in ["a", "b"] { #expect(await pair.watches[node]?.links.all == ["br0", "eth4"]) }
+        #expect(try await pair.reader.observe().paths?.links == ["br0", "eth4"])
+        try pair.define(other, on: "a")
+        await pair.run()
+        #expect(await pair.watches["b"]?.links.all == ["br0", "eth4"])
+    }
+
     @Test func aMigrationThatOutlivesItsTimeoutIsAwaited() async throws {
         let pair = try await GuestPair()
         try await pair.cluster.blockGuest()

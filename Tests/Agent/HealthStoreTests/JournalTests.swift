@@ -49,14 +49,14 @@ import Testing
         for number in 0..<40 { #expect(await journal.keep(record(number))) }
         #expect(directory.names == ["journal", "journal.1"])
         var seen: [Double] = []
-        journal.eachRecord { seen.append($0.wall) }
+        await journal.eachRecord { seen.append($0.wall) }
         #expect(seen.last == 39 && seen.count > 10)
         #expect(seen == (40 - seen.count..<40).map(Double.init))
         // Without a file what is in memory is all there is.
         let blind = Journal(path: directory.file("none/journal"), tailLimit: 5)
         blind.note(record(1))
         seen = []
-        blind.eachRecord { seen.append($0.wall) }
+        await blind.eachRecord { seen.append($0.wall) }
         #expect(seen == [1])
     }
 

@@ -170,6 +170,31 @@ import Testing
         #expect(health(lost: [10, 0, 0, 1], other: [10, 0, 0, 2], named: "eth0") == .red)
     }
 
+    @Test func theUplinkOfTheGuestsIsALinkOfTheService() {
+        /// eth0 has lost its carrier, and every other link has one.
+        func assess(_ guests: [String]?, _ links: [String: [Carried]]) -> Assessment {
+            var bench = Bench(book: .standard)
+            bench.assessor.workloadUses(WorkloadPaths(links: guests))
+            for (name, carries) in links {
+                let component = Component(kind: .nic, id: name, name: name)
+                bench.find(Measurement(component: component, states: [name == "eth0" ? .carrierLost : .carrierUp]))
+                bench.uses[name] = DeviceUse(
+                    component: component, carries: carries,
+                    networks: name == "eth0" ? [LinkNetwork(link: name, address: [10, 0, 0, 1], bits: 24)] : nil)
+            }
+            return bench.passes(6)
+        }
+        let (bridge, vlan) = (Carried(kind: .bridge, name: "br0"), Carried(kind: .vlan, name: "eth0.7"))
+        let single = assess(["br0"], ["eth0": [bridge], "br0": []])
+        #expect(single.health == .red)
+        #expect(assess(["br0"], ["eth0": [vlan, bridge], "eth0.7": [bridge], "br0": []]).health == .red)
+        #expect(assess(["eth0"], ["eth0": []]).health == .red)
+        #expect(assess(nil, ["eth0": [bridge], "br0": []]).health == .yellow)
+        #expect(assess(["virbr0"], ["eth0": [bridge], "br0": []]).health == .yellow)
+        let double = assess(["br0"], ["eth0": [bridge], "eth1": [bridge], "br0": []])
+        #expect(double.health == .yellow)
+    }
+
     @Test func twoFailingDrivesOfTwoMirrorsAreDegraded() {
         let assessment = assessment(
             and: Bench.drive("sdb", states: [.smartFailed]), [Self.mirror()],

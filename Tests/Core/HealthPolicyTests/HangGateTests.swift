@@ -75,6 +75,14 @@ import Testing
         #expect(isEnough ? fences(decision) : isRefused(decision, by: .replicaInSync), "\(decision.gate)")
     }
 
+    @Test func anUpToDateDRBDCopyIsNotEnoughWithProtocolA() {
+        let decision = decide {
+            Self.addDatabase("ocf:linbit:drbd", ["master-db": "10000"], to: &$0)
+            $0.faults = [Check(.drbdProtocol, subject: "node-a/db", affects: .crashRecovery, "db can lose writes")]
+        }
+        #expect(isRefused(decision, by: .replicaInSync))
+    }
+
     @Test(arguments: [false, true])
     func aStandbyStaysOnWhileItsPacemakerAnswers(isSilent: Bool) {
         let decision = decide { view in

@@ -6,7 +6,7 @@ import shutil
 import signal
 from collections.abc import Iterator
 
-from .. import network, preflight, profile
+from .. import network, preflight, profile, settings
 from .. import node as nodes
 from ..shell import LabError, run, wait_for
 from .resources import PATIENCE
@@ -60,17 +60,28 @@ def plug_in(node: str) -> None:
     add_bridge(node)
 
 
+def set_uplink(node: str, state: str) -> None:
+    """Sets the switch's port "up" or "down"."""
+    network.in_switch(["ip", "link", "set", f"v{node[-1]}3", state])
+
+
+def watch_uplinks() -> None:
+    """Unlike a physical port, a veth is measured only if it has a role. This one says nothing of the guests."""
+    for node in profile.PAIR:
+        settings.change(node, {"nic": {"replication": ["eth3"]}})
+
+
 def add_bridge(node: str) -> None:
     nodes.enter(node, ["ip", "link", "add", BRIDGE, "up", "type", "bridge", "forward_delay", "0"])
     nodes.enter(node, ["ip", "link", "set", "eth3", "master", BRIDGE, "up"])
 
 
-def set_tcp(node: str, settings: dict[str, str]) -> dict[str, str]:
+def set_tcp(node: str, values: dict[str, str]) -> dict[str, str]:
     """Sets net.ipv4.tcp_* in the node's network namespace. Returns the earlier values."""
     script = 'cat "$0" && echo "$1" >"$0"'
     return {
         name: nodes.enter(node, ["sh", "-c", script, f"/proc/sys/net/ipv4/tcp_{name}", value]).stdout.strip()
-        for name, value in settings.items()
+        for name, value in values.items()
     }
 
 

@@ -1,4 +1,4 @@
-"""A virtual machine under ocf:heartbeat:VirtualDomain, configured by the shipped example, with its client."""
+"""A virtual machine under Pacemaker, configured by the shipped example, with its client."""
 
 import contextlib
 import re

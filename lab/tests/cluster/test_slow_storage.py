@@ -26,7 +26,6 @@ EVERYTHING = (
 # The daemon names the needed drives twice a minute, after the probe's second pass.
 UNTIL_WATCHED = 45
 
-# One at a time: mkfs looks at every loop device, and would wait for the hung one of another lab.
 pytestmark = [pytest.mark.slow, pytest.mark.spoils_lab, pytest.mark.xdist_group("heavy")]
 
 
@@ -60,6 +59,10 @@ def watched(drill: Drill) -> None:
 
 def rules(node: str) -> list[str]:
     return [finding["rule"] for finding in agent.status(node).raw["assessment"]["findings"]]
+
+
+def fencing_history(node: str) -> str:
+    return str(nodes.enter(node, ["stonith_admin", "--history", "*", "--output-as", "xml"]).stdout)
 
 
 def restart_cluster(node: str) -> None:
@@ -221,18 +224,99 @@ def test_pg_hang_is_left(drill: Drill, disks: contextlib.ExitStack, case: str) -
             drill.note(f"all {client.check_rows(primary)} acknowledged rows are on {primary}")
 
 
-@pytest.mark.seconds(240)
-def test_vm_disk_hangs(drill: Drill, disks: contextlib.ExitStack) -> None:
-    source = drill.active()
+def restarted(drill: Drill, machine: vm.Machine, source: str, off: int) -> None:
     target = profile.other(source)
-    with disk_of(disks, source, "libvirt") as disk, vm.running(source) as machine:
+    started = machine.wait_on(target)
+    drill.mark("guest restarted", started)
+    drill.check(off < started, f"the guest ran on {target} before {source} was off")
+    machine.check_hosts(source, target)
+    drill.note(f"all {machine.check_replica(target)} acknowledged writes are on {target}")
+
+
+@pytest.mark.seconds(240)
+@pytest.mark.parametrize("what", ["data", "everything", "everything-on-dc"])
+def test_vm_hangs(drill: Drill, disks: contextlib.ExitStack, what: str) -> None:
+    source, target = profile.PAIR
+    with disk_of(disks, source, "libvirt", *(() if what == "data" else EVERYTHING)) as disk:
+        for node in {"data": [], "everything": [source], "everything-on-dc": [source, target]}[what]:
+            restart_cluster(node)
+        with vm.running(source) as machine:
+            watched(drill)
+            restarted(drill, machine, source, powered_off(drill, disk, source, blocks_programs=what != "data"))
+
+
+@pytest.mark.seconds(240)
+def test_vm_both_hang(drill: Drill, disks: contextlib.ExitStack) -> None:
+    source, target = profile.PAIR
+    with disk_of(disks, source, "libvirt") as own, disk_of(disks, target, "libvirt") as other:
+        with vm.running(source) as machine:
+            watched(drill)
+            # A request of its own on each, because the guest's may wait for the other copy.
+            with own.hung(), other.hung(), own.read(), other.read():
+                drill.inject("both disks hang")
+                time.sleep(70)
+                wait_alarm(drill, target, f"{source} is not powered off")
+                drill.stays("both nodes run", 10, lambda: all(map(nodes.running, profile.PAIR)))
+            machine.client.wait_served()
+            drill.stays("both nodes run", 35, lambda: all(map(nodes.running, profile.PAIR)))
+            machine.check_uninterrupted(source)
+
+
+@pytest.mark.seconds(260)
+@pytest.mark.parametrize("step", ["reported", "ordered"])
+@pytest.mark.parametrize("kind", ["pg", "vm"])
+def test_hang_ends(drill: Drill, disks: contextlib.ExitStack, kind: str, step: str) -> None:
+    """Until the order is given, the end of the hang prevents it. After that the power goes, and no write is lost."""
+    source, target = profile.PAIR
+    with disk_of(disks, source, "postgresql" if kind == "pg" else "libvirt") as disk:
+        with (postgresql if kind == "pg" else vm).running(source) as workload:
+            client = workload if kind == "pg" else workload.client
+            watched(drill)
+            with disk.hung():
+                drill.inject(f"{disk.name} of {source} hangs")
+                time.sleep(68)
+                if step == "reported":
+                    nodes.signal_process(target, "forewarnd", signal.SIGSTOP)
+                    time.sleep(17)
+                else:
+                    bmc.hang(source)
+                    drill.until("the order", lambda: "pending" in fencing_history(target), 40, 0.5)
+            drill.mark("the hang ends")
+            if step == "reported":
+                nodes.signal_process(target, "forewarnd", signal.SIGCONT)
+                client.wait_served()
+                drill.stays("both nodes run", 40, lambda: all(map(nodes.running, profile.PAIR)))
+                count = workload.check_rows(source) if kind == "pg" else workload.check_replica(target)
+                drill.note(f"all {count} acknowledged writes are there")
+                return
+            client.wait_served()
+            bmc.resume(source)
+            off = drill.power_confirmed(source, 90)[0]
+            if kind == "vm":
+                restarted(drill, workload, source, off)
+            else:
+                client.wait_on(target, off)
+                drill.note(f"all {client.check_rows(target)} acknowledged rows are on {target}")
+
+
+@pytest.mark.seconds(180)
+def test_disk_is_backed_up(drill: Drill, disks: contextlib.ExitStack) -> None:
+    """Its file system is frozen for longer than a hang may last, while a backup reads the disk at its limit."""
+    active = drill.active()
+    with disk_of(disks, active, "redis") as disk:
         watched(drill)
-        off = powered_off(drill, disk, source)
-        started = machine.wait_on(target)
-        drill.mark("guest restarted", started)
-        drill.check(off < started, f"the guest ran on {target} before {source} was off")
-        machine.check_hosts(source, target)
-        drill.note(f"all {machine.check_replica(target)} acknowledged writes are on {target}")
+        disk.limit(20)
+        with disk.read():
+            nodes.enter(active, ["fsfreeze", "--freeze", "/var/lib/redis"])
+            try:
+                drill.inject("the file system is frozen")
+                nodes.enter(active, ["sh", "-c", "setsid --fork touch /var/lib/redis/waits >/dev/null 2>&1"])
+                drill.stays("a green node", 100, lambda: agent.status(active).health == "green")
+            finally:
+                nodes.enter(active, ["fsfreeze", "--unfreeze", "/var/lib/redis"])
+        disk.limit(0)
+        drill.holds_still_after(drill.t0, 5)
+        wait_protected(drill)
 
 
 @pytest.mark.seconds(650)

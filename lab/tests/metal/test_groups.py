@@ -27,6 +27,7 @@ from . import (
     upkeep,
     vm_disks,
     vm_drbd,
+    vm_hangs,
     vm_repair,
 )
 
@@ -177,6 +178,19 @@ def test_vm_disks(perform: Perform, work: Work) -> None:
     spoiling(vm_repair.undo),
 )
 def test_vm_repair(perform: Perform, work: Work) -> None:
+    perform(work)
+
+
+@pytest.mark.stage(Stage.GUEST)
+@drills(
+    vm_drbd.protect,
+    vm_hangs.root_hangs,
+    vm_hangs.standby_root_hangs,
+    vm_hangs.standby_disk_hangs,
+    vm_hangs.dead_link,
+    spoiling(vm_hangs.busy_storage),
+)
+def test_vm_hangs(perform: Perform, work: Work) -> None:
     perform(work)
 
 

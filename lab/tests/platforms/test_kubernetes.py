@@ -276,6 +276,16 @@ def test_a_lost_gpu_drains_the_node_and_its_messages_name_kubernetes(cluster):
     server.forewarn("clear")
 
 
+def test_a_hung_drive_drains_the_node(cluster):
+    server = cluster.hardware["n1"]
+    cluster.deploy("store")
+    with server.slow_drive() as disk, disk.hung():
+        time.sleep(60)
+        assert server.verdict()["state"] != "failing"
+        cluster.wait_until_moved("store")
+        assert disk.name in server.forewarn("status", "--verbose")
+
+
 def test_the_probes_pass_and_the_metrics_show_a_drain(cluster):
     cluster.deploy("cache", volumes=[{"name": "files", "hostPath": {"path": "/srv"}}])
     cluster.overheat()

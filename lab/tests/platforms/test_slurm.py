@@ -1,5 +1,6 @@
 """`make test-slurm`: Debian's slurmctld, slurmd and munged, with real daemons and simulated BMCs."""
 
+import contextlib
 import subprocess
 import time
 from pathlib import Path
@@ -153,6 +154,18 @@ def test_a_lost_gpu_drains_the_node_and_its_messages_name_slurm(cluster):
     with pytest.raises(RuntimeError, match=r"scontrol\s+update\s+nodename=c3"):
         server.forewarn("drain")
     server.forewarn("clear")
+
+
+@pytest.mark.parametrize("fault", ["hangs", "crawls"])
+def test_a_slow_drive_drains_the_node(cluster, fault):
+    server = cluster.hardware["c3"]
+    with server.slow_drive() as disk, disk.hung() if fault == "hangs" else contextlib.nullcontext():
+        if fault == "crawls":
+            disk.limit(1)
+        time.sleep(60 if fault == "hangs" else 290)
+        assert not cluster.drained()
+        until("the drain", lambda: cluster.state("c3").startswith("drained|forewarn: "))
+        assert disk.name in cluster.state("c3")
 
 
 def test_shadow_mode_says_what_it_would_do(cluster):

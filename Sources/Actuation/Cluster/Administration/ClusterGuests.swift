@@ -59,7 +59,7 @@ package struct ClusterGuests {
     }
 
     /// The cluster's floating addresses.
-    var addresses: [String] {
+    package var addresses: [String] {
         reading.cib.primitives.filter { $0.agent.isAddress }.compactMap {
             $0.parameters[$0.agent.addressParameter ?? ""].flatMap(InternetAddress.parse).flatMap(InternetAddress.text)
         }
@@ -79,6 +79,9 @@ package struct ClusterGuests {
         }
         return found
     }
+
+    /// A guest's parameters decide where its migration goes, so the resource agent tries no other link.
+    package var haveOwnRoute: Bool { guests.contains(where: \.hasOwnRoute) }
 
     /// How a migration of the guest would reach libvirt on another node.
     package func uri(of node: String, for id: String) -> String? { layout?.guests.first { $0.id == id }?.uri(of: node) }

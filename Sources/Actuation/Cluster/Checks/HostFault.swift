@@ -5,7 +5,7 @@ package struct HostFault: Equatable, Sendable {
     package static let attribute: String = "forewarn-host-faults"
 
     private enum Kind: CaseIterable {
-        case login, asynchronous, definition, unfenced, stockAgent, databaseSetting, unconfirmedBMC
+        case login, asynchronous, definition, unfenced, stockAgent, stockGuestAgent, databaseSetting, unconfirmedBMC
 
         var code: CheckCode {
             switch self {
@@ -14,6 +14,7 @@ package struct HostFault: Equatable, Sendable {
             case .definition: .guestDefinition
             case .unfenced: .drbdFencing
             case .stockAgent: .databaseAgent
+            case .stockGuestAgent: .guestAgent
             case .databaseSetting: .databaseSetting
             case .unconfirmedBMC: .enrolment
             }
@@ -46,6 +47,7 @@ package struct HostFault: Equatable, Sendable {
                     let fault: HostFault = HostFault(check: CheckCode(rawValue: parts[0]), subject: parts[1]),
                     fault.kind != .login || nodes.contains(fault.subject),
                     fault.kind != .definition || guests.contains(fault.subject), fault.kind != .stockAgent,
+                    fault.kind != .stockGuestAgent,
                     fault.kind != .databaseSetting || cib.primitives.contains(where: { $0.id == fault.database })
                 else { return nil }
                 return fault.check(on: node, cause: checks[node]?.entries[fault.subject]?.cause ?? "")
@@ -54,11 +56,11 @@ package struct HostFault: Equatable, Sendable {
         return faults + stockAgents(in: cib) + guests.compactMap { GuestChecks.disagreements(of: $0, among: checks) }
     }
 
-    /// The nodes that have not said that they could run Forewarn's agent for a database under a stock agent.
+    /// The nodes that have not said that they could run Forewarn's agent for a resource under a stock agent.
     package static func nodesWithoutAgent(for id: String, in cib: CIBReading) -> [String] {
-        cib.memberNames.filter {
-            cib.transientAttributes(of: $0)[attribute]?.split(separator: " ").contains("\(Kind.stockAgent.code):\(id)")
-                != true
+        let kind: Kind = cib.resources[id]?.agent.isGuest == true ? .stockGuestAgent : .stockAgent
+        return cib.memberNames.filter {
+            cib.transientAttributes(of: $0)[attribute]?.split(separator: " ").contains("\(kind.code):\(id)") != true
         }
     }
 
@@ -89,7 +91,7 @@ package struct HostFault: Equatable, Sendable {
             case .definition: cause.isEmpty ? "\(subject) has failed its check on \(node)" : cause
             case .unfenced: "DRBD resource \(subject) on \(node) has no working fencing"
             case .unconfirmedBMC: "the BMC of \(subject) does not have the UUID of \(node)"
-            case .stockAgent: Self.stockAgent(of: subject).summary
+            case .stockAgent, .stockGuestAgent: Self.stockAgent(of: subject).summary
             case .databaseSetting:
                 "\(database) on \(node) is not set up for failover (\(subject.dropFirst(database.count + 1)))"
             }

@@ -9,7 +9,15 @@ struct DomainDefinition {
         let isHuge = xml.element(at: ["memoryBacking", "hugepages"]) != nil
         let memory = (isHuge ? nil : xml.child("currentMemory")) ?? xml.child("memory")
         return GuestInventory.Domain(
-            memoryMiB: (Int(memory?.text ?? "") ?? 0) / 1024, hugePages: isHuge ? true : nil, obstacle: obstacle)
+            memoryMiB: (Int(memory?.text ?? "") ?? 0) / 1024, hugePages: isHuge ? true : nil, obstacle: obstacle,
+            links: links.isEmpty ? nil : links)
+    }
+
+    /// A running domain also names the bridge behind a libvirt network.
+    private var links: [String] {
+        devices.filter { $0.name == "interface" && $0.child("link")?["state"] != "down" }.compactMap {
+            $0.child("source")?[$0["type"] == "direct" ? "dev" : "bridge"]
+        }
     }
 
     /// All but the processor.

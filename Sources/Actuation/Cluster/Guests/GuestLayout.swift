@@ -12,6 +12,8 @@ struct GuestLayout: Sendable {
     let view: ClusterView
     /// The guests whose move would be a restart on other disks than they write to now.
     private(set) var unsafeToRestart: Set<String> = []
+    /// By resource: the names that its domain may have in libvirt.
+    private(set) var domainNames: [String: [String]] = [:]
     private let checked: GuestChecks
     private let checkRequest: String?
     private var outdated: [String] = []
@@ -28,6 +30,7 @@ struct GuestLayout: Sendable {
         checkRequest = cib.transientAttributes(of: view.localNode)[GuestChecks.request]
         checked = GuestChecks(of: view.localNode, in: cib)
         for guest in ManagedGuest.all(in: cib) {
+            domainNames[guest.id] = guest.domainNames
             let bans: [String] = view.constraints.filter {
                 $0.id.hasPrefix(GuestChecks.outdatedPrefix) && $0.resources.contains(guest.id)
             }.compactMap(\.node).filter { view.node(named: $0)?.online == true }

@@ -21,6 +21,8 @@ struct Guest: Sendable {
     var remoteURI: String = ""
     /// Added to the first label of the target's name.
     var networkSuffix: String = ""
+    /// Its parameters decide where a migration goes. integrations/pacemaker/VirtualDomain has the same rule.
+    var hasOwnRoute: Bool = false
 
     var id: String { view.resource }
     var migrates: Bool { view.migrationTimeout != nil }
@@ -67,6 +69,9 @@ struct GuestReading {
             given["remoteuri"]
             ?? "qemu\(transport.isEmpty ? "" : "+")\(transport)://\(user)\(user.isEmpty ? "" : "@")%n/system"
         if given["remoteuri"] == nil { guest.networkSuffix = given["migration_network_suffix"] ?? "" }
+        guest.hasOwnRoute =
+            given["remoteuri"] != nil || !guest.networkSuffix.isEmpty || given["migrateuri"] ?? "tcp://%n" != "tcp://%n"
+            || ["--migrateuri", "--p2p"].contains { given["migrate_options"]?.contains($0) == true }
         let allowed = primitive.meta["allow-migrate"]
         let blocks = OperationSettings("migrate_to", of: primitive, in: cib).value("on-fail")?.lowercased() == "block"
         if PacemakerBoolean.holds(allowed) {

@@ -28,6 +28,8 @@ struct GuestInventory: Codable, Equatable, Sendable {
         var storageObstacle: String?
         /// A writable image on a local file system, which libvirt migrates only with further options.
         var localImage: String?
+        /// The host's bridges and interfaces that it is attached to.
+        var links: [String]?
     }
 
     /// The active domains, by name.

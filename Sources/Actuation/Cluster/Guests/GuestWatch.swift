@@ -8,6 +8,7 @@ package actor GuestWatch {
     private var survey: HostSurvey
     private var exchange: ReportExchange
     private var layout: GuestLayout?
+    private(set) var links: GuestLinks = GuestLinks()
     private var abort: ServiceSignal?
     private var check: ServiceSignal?
     /// Starts the same service. Its path unit watches libvirt too, but misses a change while the service is ending.
@@ -39,6 +40,7 @@ package actor GuestWatch {
     /// Takes the guests of a new observation and returns them with their readiness.
     func observe(_ layout: GuestLayout?) -> [GuestView]? {
         self.layout = layout
+        links.update(layout, exchange.reports(at: clock.now()) ?? [:])
         if layout != nil { wakeUps.continuation.yield() }
         return guests
     }
@@ -50,11 +52,11 @@ package actor GuestWatch {
         check?.update(reasons: layout?.reasonsToCheckHost ?? [])
     }
 
-    /// Changes with the guests' readiness.
+    /// Changes with the guests' readiness and links.
     var state: String {
         (guests ?? []).flatMap { guest in
             guest.readiness.filter { $0.value != .ready }.map { "\(guest.resource) \($0.key) \($0.value)" }
-        }.sorted().joined()
+        }.sorted().joined() + (links.all ?? []).joined(separator: " ")
     }
 
     var guests: [GuestView]? {
@@ -134,5 +136,6 @@ package actor GuestWatch {
             asked: Set(reports.filter { $0.key != local }.flatMap(\.value.inventory.needs.values)), at: clock.now())
         try? await exchange.publish(report, as: local, at: clock.now())
         (self.exchange, self.survey) = (exchange, survey)
+        links.update(self.layout, exchange.reports(at: clock.now()) ?? [:])
     }
 }

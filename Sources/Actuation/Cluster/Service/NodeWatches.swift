@@ -36,6 +36,7 @@ package actor NodeWatches {
         var view: ClusterView = observed
         let layout: GuestLayout? = GuestLayout(cib: cib, view: view)
         view.guests = await guests?.observe(layout) ?? layout?.guests.map(\.view)
+        view.paths?.links = await guests?.links.all
         view = await outside?.describing(view, cib) ?? view
         if let faults: [Check] = await crashes?.observe(view, cib) { view.faults = faults.isEmpty ? nil : faults }
         view = records?.outages.describing(view, cib) ?? view

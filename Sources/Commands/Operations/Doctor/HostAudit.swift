@@ -34,6 +34,7 @@ package struct HostAudit {
         var found: HostFindings = await HostFindings(node: local, diagnoses: DRBDCheck().diagnoses(cib))
         found.diagnoses += await DatabaseAudit(cib: cib, local: local).diagnoses()
         found.diagnoses += SystemUUID.read().map { DeviceBinding(node: local, machine: $0).diagnoses(in: cib) } ?? []
+        found.diagnoses += GuestAgent.diagnoses(in: cib)
         // Doctor and the actuator report a scheduler that fails.
         guard cib.primitives.contains(where: { $0.agent.isGuest }),
             let guests: ClusterGuests = try? await ClusterGuests(from: local, in: cib, runner: node.runner)
@@ -42,6 +43,11 @@ package struct HostAudit {
         let deadline: Duration = max(patience * 3, .seconds(30))
         // The files come last, so that their results are not outdated by a slow login.
         found.diagnoses += await MigrationLoginCheck.diagnoses(guests.targets, from: local, deadline: deadline)
+        // It needs a mount namespace, which the unit of check-host does not allow.
+        if upkeep == nil {
+            found.diagnoses += await MigrationLinkCheck(guests: guests, cib: cib, local: local, deadline: deadline)
+                .diagnoses()
+        }
         let facts: GuestFacts = await GuestFacts(guests, in: cib, hypervisor: Hypervisor(deadline: deadline))
         let copies: GuestAudit.Copies = await upkeep?.spreadFirmware(facts, among: guests, cib) ?? [:]
         let audit: GuestAudit = GuestAudit(facts, in: cib, of: local, copies: copies, hasHook: LibvirtHook.isInstalled)

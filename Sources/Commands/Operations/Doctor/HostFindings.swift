@@ -18,7 +18,10 @@ struct HostFindings {
 
     func publish(in cluster: ClusterAccess) async throws {
         let cib: CIBReading = try await cluster.read()
-        let faults: [HostFault] = failures.compactMap { HostFault(check: $0.code, subject: $0.subject) }
+        // The warning tells the other nodes that this one has Forewarn's agent for guests.
+        let faults: [HostFault] = (failures + diagnoses.filter { $0.code == .guestAgent }).compactMap {
+            HostFault(check: $0.code, subject: $0.subject)
+        }
         try await cluster.publish(GuestChecks.attribute, as: guests.text, of: node, in: cib)
         try await cluster.publish(HostFault.attribute, as: HostFault.text(of: faults), of: node, in: cib)
     }

@@ -1,4 +1,4 @@
-/// A virtual machine under `ocf:heartbeat:VirtualDomain`: how Pacemaker would move it, and whether other nodes can take it.
+/// A virtual machine under a `VirtualDomain` resource: how Pacemaker would move it, and whether other nodes can take it.
 package struct GuestView: Codable, Equatable, Sendable {
     /// What another node's libvirt reports about taking the guest.
     package enum Readiness: Codable, Equatable, Sendable {

@@ -6,11 +6,16 @@ package struct WorkloadPaths: Codable, Equatable, Sendable {
     package var untold: [String]
     /// Of the address resources that are meant to run; nil without any.
     package var addresses: [ServiceAddress]?
+    /// The bridges and other interfaces that the cluster's guests are attached to, in order; nil without any.
+    package var links: [String]?
 
-    package init(named: [String] = [], untold: [String] = [], addresses: [ServiceAddress]? = nil) {
+    package init(
+        named: [String] = [], untold: [String] = [], addresses: [ServiceAddress]? = nil, links: [String]? = nil
+    ) {
         self.named = named
         self.untold = untold
         self.addresses = addresses
+        self.links = links
     }
 }
 

@@ -129,6 +129,9 @@ enum SweepLimit: String, CaseIterable, Sendable {
     case hang = "A needed drive or its controller hangs"
     case lossyHang =
         "A drive hangs under an asynchronous database, under PAF, or on both nodes, or a shared drive hangs"
+    /// The drills in test_guest_links.py have these.
+    case uplink = "The last uplink of a guest's bridge dies"
+    case onlyLink = "The link that dies also carries a guest's only way to migrate, or its replication"
 }
 
 extension World {

@@ -16,6 +16,11 @@ struct GuestPlan {
         actions.append(action)
     }
 
+    mutating func add(_ other: GuestPlan) {
+        lines += other.lines
+        actions += other.actions
+    }
+
     func apply() async throws {
         for action in actions { try await action() }
     }

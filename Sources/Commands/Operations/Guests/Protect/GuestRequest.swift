@@ -56,8 +56,10 @@ package struct GuestRequest {
         async throws -> GuestPlan?
     {
         let cib: CIBReading = try await Self.read(node.cluster, onceJoined: local)
-        let plan: GuestPlan =
-            if undoes {
+        var plan: GuestPlan =
+            if let swap: GuestPlan = agentPlanAlone(undoes: undoes, cib, node.cluster) {
+                swap
+            } else if undoes {
                 try await GuestRelease(request: self, cib: cib, local: local, cluster: node.cluster).plan()
             } else if addedDisk != nil || resize != nil {
                 try await planDiskChange(cib, local: local, on: node)
@@ -66,9 +68,28 @@ package struct GuestRequest {
                     request: self, cib: cib, local: local, cluster: node.cluster, corosync: node.corosync
                 ).plan()
             }
+        // During a rolling upgrade, everything else is still possible.
+        if !undoes, addedDisk == nil, resize == nil, GuestRecord.all(in: cib).contains(where: { $0.name == name }),
+            HostFault.nodesWithoutAgent(for: resource, in: cib).isEmpty,
+            !AgentSwap(id: resource, undoes: false, cluster: node.cluster).hasBegun(in: cib),
+            let swap: GuestPlan = GuestAgent.plan(for: resource, undoes: false, in: cib, node.cluster)
+        {
+            plan.add(swap)
+        }
         guard try await plan.offer(on: console, applies: applies) else { return nil }
         if plan.changesGuest { try await spreadDefinition(from: local, node.cluster, console) }
         return plan
+    }
+
+    /// For a guest that was configured by hand, of which this command changes only the agent, and after an interruption.
+    private func agentPlanAlone(undoes: Bool, _ cib: CIBReading, _ cluster: ClusterAccess) -> GuestPlan? {
+        let guests: [ManagedGuest] = ManagedGuest.all(in: cib)
+        guard let id: String = (guests.first { $0.id == name } ?? guests.first { $0.domainNames.contains(name) })?.id,
+            addedDisk == nil, resize == nil,
+            !GuestRecord.all(in: cib).contains(where: { $0.resource == id })
+                || AgentSwap(id: id, undoes: undoes, cluster: cluster).hasBegun(in: cib)
+        else { return nil }
+        return GuestAgent.plan(for: id, undoes: undoes, in: cib, cluster)
     }
 
     private func planDiskChange(_ cib: CIBReading, local: String, on node: LocalNode) async throws -> GuestPlan {

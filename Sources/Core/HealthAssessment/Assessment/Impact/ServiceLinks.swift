@@ -1,12 +1,16 @@
 internal import HealthModel
 
-/// Matches the cluster's service addresses to network links.
+/// Matches the cluster's service addresses and its guests' networks to network links.
 enum ServiceLinks {
     /// With the cluster's addresses on the links that carry them, and without links of which only networks are known.
     static func adding(_ paths: WorkloadPaths?, to uses: [ComponentKey: DeviceUse]) -> [ComponentKey: DeviceUse] {
         let networks = uses.values.flatMap { $0.networks ?? [] }
-        guard !networks.isEmpty else { return uses }
         var result = uses
+        for link in paths?.links ?? [] {
+            for key in uplinks(of: link, in: uses) {
+                result[key]?.carries.append(Carried(kind: .service, name: "the guests on \(link)"))
+            }
+        }
         for service in paths?.addresses ?? [] {
             guard let link = Self.link(of: service, among: networks) else { continue }
             for (key, use) in uses where use.networks?.contains(where: { $0.link == link }) == true {
@@ -30,6 +34,16 @@ enum ServiceLinks {
             }
         }
         return isServed.isEmpty || isServed.values.contains(false) ? nil : true
+    }
+
+    /// Those that `link` lies on, and itself unless it is a bridge, which has a carrier as long as a guest is attached.
+    private static func uplinks(of link: String, in uses: [ComponentKey: DeviceUse]) -> [ComponentKey] {
+        let isBridge: Bool = uses.values.contains { $0.carries.contains { $0.kind == .bridge && $0.name == link } }
+        return uses.filter { key, use in
+            key.id == link
+                ? !isBridge && use.component.kind == .nic
+                : use.carries.contains { [.bridge, .bond, .vlan].contains($0.kind) && $0.name == link }
+        }.map(\.key)
     }
 
     /// The one that the resource names, or that has the narrowest network around the address. Of two that are as good neither,
