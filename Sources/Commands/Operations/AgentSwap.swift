@@ -18,21 +18,24 @@ struct AgentSwap {
 
     func hasBegun(in cib: CIBReading) -> Bool { cib.options[Self.marker] == id }
 
-    /// - Returns: the idle cluster.
-    @discardableResult func requireReady() async throws -> CIBReading {
+    static func lacksAgent(_ node: String) -> String {
+        "\(node) has not reported that it has the agent. Bring it online, upgrade Forewarn there, and run forewarn check-host on it."
+    }
+
+    func requireReady() async throws {
         guard try await cluster.waitUntilIdle(seconds: 60) else {
             throw OperationsError("Pacemaker still has pending actions. See crm_mon -1rf, and try again.")
         }
         let cib: CIBReading = try await cluster.read()
         guard !PacemakerBoolean.holds(cib.options["maintenance-mode"]) else {
-            throw OperationsError("The cluster is in maintenance mode. End that first.")
+            throw OperationsError(
+                cib.options[Self.marker].map {
+                    "The cluster is in maintenance mode, because forewarn protect was interrupted for \($0). Run that command again first."
+                } ?? "The cluster is in maintenance mode. End that first.")
         }
         if !undoes, let node: String = HostFault.nodesWithoutAgent(for: id, in: cib).first {
-            throw OperationsError(
-                "\(node) has not reported that it has the agent. Bring it online, upgrade Forewarn there, and run forewarn check-host on it."
-            )
+            throw OperationsError(Self.lacksAgent(node))
         }
-        return cib
     }
 
     /// Both closures run in maintenance mode, `finish` only if the agent was changed.

@@ -36,7 +36,7 @@ extension Forewarn {
         @Option(
             help: ArgumentHelp(
                 "Drain although this check fails: fence-path-proved, peer-better, target-ready, migration-safe, "
-                    + "outside-guests-safe, or replica-in-sync for a replica whose state is unknown. Repeatable, and recorded in the journal.",
+                    + "outside-guests-safe, storage-responds, or replica-in-sync for a replica whose state is unknown. Repeatable, and recorded in the journal.",
                 valueName: "name"))
         var skipCheck: [String] = []
 

@@ -75,12 +75,32 @@ import Testing
         #expect(isEnough ? fences(decision) : isRefused(decision, by: .replicaInSync), "\(decision.gate)")
     }
 
-    @Test func anUpToDateDRBDCopyIsNotEnoughWithProtocolA() {
-        let decision = decide {
-            Self.addDatabase("ocf:linbit:drbd", ["master-db": "10000"], to: &$0)
-            $0.faults = [Check(.drbdProtocol, subject: "node-a/db", affects: .crashRecovery, "db can lose writes")]
+    /// The copy is up to date by Pacemaker's attributes, and the simulation recovers everything.
+    @Test(arguments: [
+        (CheckCode.drbdProtocol, GateQuestion.replicaInSync), (.drbdFencing, .replicaInSync),
+        (.databaseSetting, .replicaInSync), (.databaseAgent, .replicaInSync), (.guestDefinition, .everythingMoves),
+        (CheckCode(rawValue: "of-a-later-release"), .everythingMoves),
+    ])
+    func aKnownFaultOfCrashRecoveryPreventsIt(code: CheckCode, question: GateQuestion) {
+        func decision(_ affects: Check.Effect) -> Decision {
+            decide {
+                Self.addDatabase("ocf:linbit:drbd", ["master-db": "10000"], to: &$0)
+                $0.faults = [Check(code, subject: "node-a/db", affects: affects, "db has a fault")]
+            }
         }
-        #expect(isRefused(decision, by: .replicaInSync))
+        #expect(isRefused(decision(.crashRecovery), by: question) && fences(decision(.evacuation)))
+    }
+
+    @Test func aGuestOutsideTheClusterAndADrainPreventIt() {
+        #expect(isRefused(decide { $0.nodes[0].outsideGuests = ["build"] }, by: .everythingMoves))
+        let drained = decide { view in
+            for index in view.resources.indices where view.resources[index].isWorkload {
+                view.resources[index].nodes = ["node-b"]
+            }
+            view.nodes[0].standby = true
+            view.nodes[0].stall?.isControllerSilent = true
+        }
+        #expect(isRefused(drained, by: .peerConsents))
     }
 
     @Test(arguments: [false, true])

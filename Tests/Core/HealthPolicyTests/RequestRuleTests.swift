@@ -87,6 +87,22 @@ import Testing
         #expect(bench.assessor.neededDrives(at: bench.clock.now) == [["sda"], ["sdb"]])
     }
 
+    @Test func aDriveThatIsOnlyGuessedToBeNeededIsNotWatched() {
+        var bench = MeasurementBench()
+        bench.assessor.workloadUses(WorkloadPaths(named: ["/data/pg", "/dev/sde"], untold: ["pg"]))
+        let raw = Carried(kind: .mapper, name: "raw access")
+        let uses = [
+            "sda": raw, "sdb": Carried(kind: .mount, name: "/backup"), "sdc": Carried(kind: .mount, name: "/data"),
+            "sdd": Carried(kind: .drbd, name: "r0"), "sde": raw,
+        ]
+        for (name, carried) in uses {
+            bench.find(MeasurementBench.drive(name))
+            bench.use(name, [Carried(kind: .blockDevice, name: name), carried])
+        }
+        bench.passes(3)
+        #expect(Set(bench.assessor.neededDrives(at: bench.clock.now)) == [["sdc"], ["sdd"], ["sde"]])
+    }
+
     @Test func aDriveThatTheNodeDoesNotWaitForAloneNeverMakesItRed() {
         #expect(assess([], stalled: 600).health == .green && !assess([], stalled: 600).stalls)
         #expect(assess(Self.mirror(isSpare: true), typical: 900, best: 900).health == .yellow)

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from fwlab import agent, cluster, network, profile
+from fwlab import agent, cluster, health, network, profile
 from fwlab import node as nodes
 from fwlab.drill import Drill
 from fwlab.workloads import hypervisor, resources, vm
@@ -46,6 +46,8 @@ def test_vm_uplink_dies(drill: Drill) -> None:
         hypervisor.set_uplink(source, "down")
         migrated(drill, machine, source, target)
         wait_status(drill, source, "eth3", timeout=20)
+        hypervisor.set_uplink(source, "up")
+    health.forget()
 
 
 @pytest.mark.seconds(150)
@@ -74,3 +76,27 @@ def test_vm_name_is_cut_off(drill: Drill) -> None:
         drill.inject(f"eth0 of {source} loses its carrier")
         network.set_service_links((source,), "down")
         migrated(drill, machine, source, target)
+
+
+@pytest.mark.seconds(90)
+def test_vm_without_agent(drill: Drill) -> None:
+    """The guest's node lacks Forewarn's agent, as before its upgrade. Pacemaker would take the guest for stopped."""
+    source, target = profile.PAIR
+    hide = "cp -a $0 /var/cache/agents; rm /var/cache/agents/VirtualDomain; mount --bind /var/cache/agents $0"
+    with vm.outside_cluster(source) as machine:
+        nodes.enter(source, ["sh", "-ec", hide, "/usr/lib/ocf/resource.d/forewarn"])
+        for node in profile.PAIR:
+            nodes.enter(node, ["forewarn", "protect", "vm", vm.NAME, "--transport", "tcp", "--apply"], timeout=300)
+        machine.wait_on(source)
+        drill.inject("the resource is given the agent by hand")
+        xml = f'<primitive id="{vm.NAME}" provider="forewarn"/>'
+        resources.command("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+        resources.command("cibadmin", "--modify", "--scope", "resources", "--xml-text", xml)
+        resources.command("crm_resource", "--refresh", "--resource", vm.NAME)
+        resources.wait_idle()
+        resources.command("crm_attribute", "--name", "maintenance-mode", "--delete")
+        drill.until("the refused start", lambda: "fail-count" in resources.command("crm_mon", "-1f"), 90, 1)
+        drill.check(not hypervisor.virsh(target, "list", "--name"), "the guest runs twice")
+        machine.check_uninterrupted(source)
+        resources.command("crm_resource", "--delete", "--resource", vm.NAME, "--resource-type", "primitive")
+        resources.command("crm_resource", "--cleanup")

@@ -62,7 +62,7 @@ def rules(node: str) -> list[str]:
 
 
 def fencing_history(node: str) -> str:
-    return str(nodes.enter(node, ["stonith_admin", "--history", "*", "--output-as", "xml"]).stdout)
+    return str(nodes.enter(node, ["stonith_admin", "--history", "*", "--verbose", "--output-as", "xml"]).stdout)
 
 
 def restart_cluster(node: str) -> None:
@@ -192,9 +192,9 @@ def test_pg_standby_hangs(drill: Drill, disks: contextlib.ExitStack, what: str) 
 
 
 @pytest.mark.seconds(300)
-@pytest.mark.parametrize("case", ["both", "after-standby"])
+@pytest.mark.parametrize("case", ["both", "after-standby", "asynchronous"])
 def test_pg_hang_is_left(drill: Drill, disks: contextlib.ExitStack, case: str) -> None:
-    """Both disks hang, or the standby was dropped just before. A power-off would not help."""
+    """Both disks hang, the standby was dropped just before, or commits do not wait. A power-off could lose them."""
     primary, standby = profile.PAIR
     with disk_of(disks, primary, "postgresql") as own, disk_of(disks, standby, "postgresql") as other:
         with postgresql.running(primary) as client, contextlib.ExitStack() as hang:
@@ -204,6 +204,11 @@ def test_pg_hang_is_left(drill: Drill, disks: contextlib.ExitStack, case: str) -
                 time.sleep(1)
                 # The primary waits for the standby, and would write nothing by itself.
                 postgresql.sql(primary, "SET synchronous_commit = off; CREATE TABLE pending ()")
+            elif case == "asynchronous":
+                postgresql.sql(primary, "ALTER SYSTEM SET synchronous_commit = off")
+                postgresql.sql(primary, "SELECT pg_reload_conf()")
+                nodes.enter(primary, ["forewarn", "check-host"], timeout=PATIENCE)
+                wait_status(drill, standby, "synchronous_commit")
             else:
                 postgresql.allow_replication(primary, False)
                 postgresql.sql(primary, "SELECT pg_reload_conf()")
@@ -274,10 +279,10 @@ def test_hang_ends(drill: Drill, disks: contextlib.ExitStack, kind: str, step: s
             watched(drill)
             with disk.hung():
                 drill.inject(f"{disk.name} of {source} hangs")
-                time.sleep(68)
+                time.sleep(72)
                 if step == "reported":
                     nodes.signal_process(target, "forewarnd", signal.SIGSTOP)
-                    time.sleep(17)
+                    time.sleep(13)
                 else:
                     bmc.hang(source)
                     drill.until("the order", lambda: "pending" in fencing_history(target), 40, 0.5)

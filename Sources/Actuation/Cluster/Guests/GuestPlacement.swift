@@ -36,8 +36,8 @@ package struct GuestPlacement {
             guard let last: XMLTree = cib.lastOperation(of: id, on: other) else {
                 return !isOrdered && cib.memberNames.contains(other)
             }
-            // libvirt is not installed there.
-            return last["rc-code"] != "5"
+            // "Not installed" means libvirt under the stock agent. Under Forewarn's, only the agent may be missing.
+            return last["rc-code"] != "5" || isOrdered && primitive?.agent.provider == DatabaseKind.guardProvider
         }.filter { $0 != node }
     }
 

@@ -143,9 +143,14 @@ package struct AgentReadiness {
         let failover: String =
             status.workload(on: name).isEmpty || !stall.isHung
             ? "" : " To fail over without it, run stonith_admin --fence \(name.shellWord) on another node."
+        let warning: String =
+            status.mode == .act && !stall.isHung
+            ? " After \(Int(RequestTimes.hangLimit)) s Forewarn may power \(name) off; forewarn hold prevents that."
+            : ""
         return Check(
             .readiness, subject: name, affects: .both, "a drive of \(name) has stalled", detail: stall.evidence,
-            remedy: "\(stall.isHung ? "Check" : "If that lasts, check") the drive and its controller.\(failover)",
+            remedy:
+                "\(stall.isHung ? "Check" : "If that lasts, check") the drive and its controller.\(warning)\(failover)",
             isPassing: !stall.isHung)
     }
 

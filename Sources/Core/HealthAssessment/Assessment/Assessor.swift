@@ -218,7 +218,8 @@ package struct Assessor: Sendable {
         return all
     }
 
-    /// The block devices of each drive whose hang would make this node red.
+    /// The block devices of each drive whose hang may cost this node its power: the hang would make it red, and the drive is
+    /// known to be needed.
     package func neededDrives(at now: MonotonicInstant) -> [[String]] {
         let (freshness, disks): (ProbeFreshness, MeasuredSense) = (freshness(at: now), measurements[KnownDrive.probe])
         let hang: RequestTimes = RequestTimes(
@@ -226,12 +227,11 @@ package struct Assessor: Sendable {
         let supposed: [JudgedFinding] = MeasurementFindings.lateRequests(
             disks, freshness, configuration, supposed: hang)
         let shared: SharedStorage = SharedStorage(measurements, freshness, peers: peerDrives)
+        let mounts: MountNeed = MountNeed(paths ?? WorkloadPaths(), configuration)
         return ImpactAnalysis(measurements, paths, freshness, configuration, grace: linkGrace, shared: shared)
             .weigh(configuration.overrideSet.applied(to: supposed)).filter { $0.finding.severity >= .failing }
-            .compactMap {
-                disks.uses[ComponentKey($0.finding.component)]?.use.carries.filter { $0.kind == .blockDevice }.map(
-                    \.name)
-            }
+            .compactMap { disks.uses[ComponentKey($0.finding.component)]?.use }.filter(mounts.isProved)
+            .map { $0.carries.filter { $0.kind == .blockDevice }.map(\.name) }
             .filter { !$0.isEmpty }
     }
 

@@ -76,9 +76,6 @@ extension GateKeeper {
         if let target: ReplicaState = replicas.first(where: { $0.isSource == false }) {
             return GateAnswer(.replicaInSync, .no, target.evidence)
         }
-        if let fault: Check = view.faults?.first(where: { $0.code == .drbdProtocol }) {
-            return GateAnswer(.replicaInSync, .no, fault.summary)
-        }
         let affected: [ResourceView] = view.workload(on: source) + view.unserved
         let needed: [ReplicatedResource] = view.replicated.filter { resource in
             users(of: resource).isEmpty || affected.contains { resource.dependents == nil || resource.isNeeded(by: $0) }

@@ -9,6 +9,11 @@ struct HangGate {
         .fencePathProved,
         .causeNotAnswered, .everythingMoves, .replicaInSync,
     ]
+    /// The other checks decide what these faults mean for this power-off. The hang itself causes some of them.
+    private static let judgedAnew: Set<CheckCode> = [
+        .crash, .resource, .replication, .outage, .cloneInstance, .ordering, .requires, .fenceDevice, .fenceTimeout,
+    ]
+    private static let aboutCopies: Set<CheckCode> = [.drbdProtocol, .drbdFencing, .databaseSetting, .databaseAgent]
 
     let context: DecisionContext
     let peer: NodeView
@@ -17,7 +22,7 @@ struct HangGate {
     /// A hung node without workload stays on while its Pacemaker answers, because a primary can then go on without it.
     var isCalledFor: Bool {
         stall.phase == .hung && peer.online && !peer.unclean && isOwnDuty
-            && (!context.view.workload(on: peer.name).isEmpty || stall.isControllerSilent == true)
+            && (hasWorkload || stall.isControllerSilent == true)
     }
 
     private var isOwnDuty: Bool {
@@ -33,16 +38,33 @@ struct HangGate {
             switch question {
             case .quorate: keeper.quorate(without: peer.name)
             case .peerConsents:
-                GateAnswer(
-                    question, stall.objection == nil ? .yes : .no, stall.objection ?? "\(peer.name) is in mode act")
+                GateAnswer(question, objection == nil ? .yes : .no, objection ?? "\(peer.name) is in mode act")
             case .selfGreen: PowerOffGate(context).selfGreenBesideHungPeer
             case .storageResponds: otherStall
             case .causeNotAnswered: PowerOffGate.causeNotAnswered(by: peer.name, wasFencedRecently: wasFencedRecently)
-            case .everythingMoves: recovery
-            case .replicaInSync: keeper.hasEveryWrite()
+            case .everythingMoves: knownFault(for: question) ?? recovery
+            case .replicaInSync: knownFault(for: question) ?? keeper.hasEveryWrite()
             default: nil
             }
         }
+    }
+
+    /// A drain counts as a hold: work such as a firmware update can pause the drives, and must not lose its power.
+    private var objection: String? {
+        let isDrained: Bool = peer.standby && peer.standbyMark?.owner != StandbyMark.agentOwner && !hasWorkload
+        return stall.objection ?? (isDrained ? "\(peer.name) is drained" : nil)
+    }
+
+    private var hasWorkload: Bool { !context.view.workload(on: peer.name).isEmpty }
+
+    /// What the nodes' own checks have found, and Pacemaker's simulation cannot see. A fault of a new kind counts too.
+    private func knownFault(for question: GateQuestion) -> GateAnswer? {
+        guard hasWorkload else { return nil }
+        let fault: Check? = context.view.faults?.first {
+            [.crashRecovery, .both].contains($0.affects) && !Self.judgedAnew.contains($0.code)
+                && Self.aboutCopies.contains($0.code) == (question == .replicaInSync)
+        }
+        return fault.map { GateAnswer(question, .no, $0.summary) }
     }
 
     /// A cause that the nodes share may end for all of them at once.
@@ -53,7 +75,7 @@ struct HangGate {
     }
 
     private var recovery: GateAnswer {
-        guard let lost: [String] = stall.lost else {
+        guard let lost: [String] = stall.lost.map({ $0 + (peer.outsideGuests ?? []) }) else {
             return GateAnswer(.everythingMoves, .unknown, "a crash of \(peer.name) cannot be simulated")
         }
         return lost.isEmpty

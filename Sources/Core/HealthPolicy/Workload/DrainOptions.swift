@@ -5,6 +5,7 @@ package struct DrainOptions: Equatable, Sendable {
     /// The checks that may be skipped. The others protect quorum, another operator's hold, or the plan itself.
     package static let skippable: [GateQuestion] = [
         .fencePathProved, .peerBetter, .targetReady, .migrationSafe, .replicaInSync, .outsideGuestsSafe,
+        .storageResponds,
     ]
 
     /// Resources that can run nowhere else may stop.

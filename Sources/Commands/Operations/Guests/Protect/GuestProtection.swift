@@ -89,6 +89,9 @@ struct GuestProtection {
             record.baseline = DomainMerge.baseline(of: [definition, try await survey.liveDefinition() ?? definition])
         }
         record.prepared = (record.prepared + [local]).removingDuplicates
+        record.nodesWithAgent = record.nodes.filter {
+            $0 == local ? FileName.exists(GuestAgent.path) : record.nodesWithAgent?.contains($0) == true
+        }
         let resources: GuestResources = GuestResources(record: record, cib: cib)
         try await GuestProof(resources: resources, runner: cluster.runner).require()
         plan.proof =

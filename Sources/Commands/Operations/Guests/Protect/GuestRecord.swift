@@ -1,5 +1,6 @@
 internal import Cluster
 internal import FoundationEssentials
+internal import HealthModel
 
 /// What the runs of `forewarn protect vm` on the different nodes share. It is stored in the CIB.
 struct GuestRecord: Codable, Equatable {
@@ -27,6 +28,8 @@ struct GuestRecord: Codable, Equatable {
     /// Of libvirt's definition at the adoption.
     var digest: String = ""
     var prepared: [String] = []
+    /// The nodes that have found Forewarn's resource agent. Pacemaker would not see the guest on a node without it.
+    var nodesWithAgent: [String]?
     /// nil lets the running guest decide every part, until an update records one.
     var baseline: DomainMerge.Baseline?
     /// Of the definition that `virsh edit` starts from. For a guest that was undefined while it ran, libvirt keeps offering
@@ -34,6 +37,9 @@ struct GuestRecord: Codable, Equatable {
     var editorBaseline: DomainMerge.Baseline?
 
     var awaited: [String] { nodes.filter { !prepared.contains($0) } }
+    var provider: String {
+        Set(nodes).isSubset(of: nodesWithAgent ?? []) ? DatabaseKind.guardProvider : "heartbeat"
+    }
     /// Those that the guest uses.
     var replicated: [Replicated] {
         (drbd.map { [Replicated(name: name, layout: $0)] } ?? []) + (addedDisks ?? []).filter { $0.prepared == nil }

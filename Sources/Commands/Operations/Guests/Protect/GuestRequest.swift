@@ -70,11 +70,14 @@ package struct GuestRequest {
             }
         // During a rolling upgrade, everything else is still possible.
         if !undoes, addedDisk == nil, resize == nil, GuestRecord.all(in: cib).contains(where: { $0.name == name }),
-            HostFault.nodesWithoutAgent(for: resource, in: cib).isEmpty,
             !AgentSwap(id: resource, undoes: false, cluster: node.cluster).hasBegun(in: cib),
             let swap: GuestPlan = GuestAgent.plan(for: resource, undoes: false, in: cib, node.cluster)
         {
-            plan.add(swap)
+            if let node: String = HostFault.nodesWithoutAgent(for: resource, in: cib).first {
+                plan.notes.append("\(name) keeps the stock resource agent. \(AgentSwap.lacksAgent(node))")
+            } else {
+                plan.add(swap)
+            }
         }
         guard try await plan.offer(on: console, applies: applies) else { return nil }
         if plan.changesGuest { try await spreadDefinition(from: local, node.cluster, console) }

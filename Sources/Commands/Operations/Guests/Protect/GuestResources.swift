@@ -126,7 +126,7 @@ struct GuestResources {
         }
         operations.append(operation("monitor", of: id, timeout: 120, interval: 30))
         return XMLTree(
-            "primitive", ["id": id, "class": "ocf", "provider": DatabaseKind.guardProvider, "type": "VirtualDomain"],
+            "primitive", ["id": id, "class": "ocf", "provider": record.provider, "type": "VirtualDomain"],
             [
                 Self.set("instance_attributes", of: id, parameters), Self.set("meta_attributes", of: id, meta),
                 XMLTree("operations", [:], operations),

@@ -34,6 +34,14 @@ struct MountNeed: Sendable {
         }
     }
 
+    /// Whether something shows that it is needed. Writes alone do not, and neither does a resource that may use any mount.
+    func isProved(_ use: DeviceUse) -> Bool {
+        use.carries.contains { carried in
+            [.drbd, .swap].contains(carried.kind) || carried.kind == .mount && isNamed(carried.name, in: use)
+                || named.contains { Self.names($0, device: carried.name) }
+        }
+    }
+
     /// Why a mount is not needed, and how to say otherwise.
     func words(ofIdle mount: String) -> String {
         isDisowned(mount)

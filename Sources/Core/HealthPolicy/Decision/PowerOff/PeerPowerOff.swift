@@ -126,7 +126,8 @@ struct PeerPowerOff: Equatable, Sendable {
         let isLossy: Bool = gate.closed.contains { [.replicaInSync, .everythingMoves].contains($0.question) }
         let obstacle: String? =
             gate.isOpen
-            ? setbacks[nonce] ?? (phase == .failed ? "The attempt has failed." : nil) : "Reason: \(gate.obstacles)."
+            ? setbacks[nonce] ?? (phase == .failed ? "The attempt has failed." : nil)
+            : "Reason: \(gate.obstacles)\(gate.obstacles.hasSuffix(".") ? "" : ".")"
         let purpose: String =
             isLossy
             ? "Repair the drive if you can. Otherwise you can fail over by hand, at that cost"
