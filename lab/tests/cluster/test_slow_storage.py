@@ -91,6 +91,9 @@ def recovered(drill: Drill, node: str) -> None:
     wait_status(drill, profile.other(node), "because a drive or its controller hung", f"forewarn recover {node}")
     nodes.power(node, "on")
     drill.health(node, "green", PATIENCE)
+    # Until then it may have the CIB from before its directories were moved.
+    both = f"Online: [ {' '.join(profile.PAIR)} ]"
+    drill.until("its join", lambda: both in nodes.enter(node, ["crm_mon", "-1"], check=False).stdout, PATIENCE, 1)
 
 
 def program_pages(node: str) -> tuple[int, int]:
