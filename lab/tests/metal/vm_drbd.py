@@ -45,7 +45,7 @@ def start_agents(server: Server) -> None:
     """With the probes' default intervals and fewer heartbeats, which leaves processor time for libvirt."""
     text = server.run(f"cat {profile.FILE}") + "\n"
     server.write(profile.FILE, text.replace(profile.senses(), "").replace("[cluster]\n", f"[cluster]\n{HEARTBEAT}"))
-    server.run(f"systemctl start {UNITS} forewarn-monitor", 300)
+    server.run(f"systemctl start {UNITS} forewarn-monitor forewarn-stall", 300)
     server.run(f"systemctl is-active {TIMER} && systemctl mask --now --no-reload {TIMER}")
 
 
