@@ -39,14 +39,18 @@ package struct HostAudit {
         guard cib.primitives.contains(where: { $0.agent.isGuest }),
             let guests: ClusterGuests = try? await ClusterGuests(from: local, in: cib, runner: node.runner)
         else { return found }
-        let patience: Duration = (try? Configuration.load(path: configurationPath))?.cluster.callDeadline ?? .zero
+        let configuration: Configuration? = try? Configuration.load(path: configurationPath)
+        let patience: Duration = configuration?.cluster.callDeadline ?? .zero
         let deadline: Duration = max(patience * 3, .seconds(30))
         // The files come last, so that their results are not outdated by a slow login.
         found.diagnoses += await MigrationLoginCheck.diagnoses(guests.targets, from: local, deadline: deadline)
         // It needs a mount namespace, which the unit of check-host does not allow.
         if upkeep == nil {
-            found.diagnoses += await MigrationLinkCheck(guests: guests, cib: cib, local: local, deadline: deadline)
-                .diagnoses()
+            found.diagnoses += await MigrationLinkCheck(
+                guests: guests, cib: cib, local: local, services: configuration?.senses.nic.service ?? [],
+                deadline: deadline
+            )
+            .diagnoses()
         }
         let facts: GuestFacts = await GuestFacts(guests, in: cib, hypervisor: Hypervisor(deadline: deadline))
         let copies: GuestAudit.Copies = await upkeep?.spreadFirmware(facts, among: guests, cib) ?? [:]

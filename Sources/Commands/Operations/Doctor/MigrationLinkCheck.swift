@@ -8,12 +8,18 @@ struct MigrationLinkCheck {
     let guests: ClusterGuests
     let cib: CIBReading
     let local: String
+    /// `nic.service`: interfaces, addresses and networks.
+    let services: [String]
     let deadline: Duration
 
     func diagnoses() async -> [Check] {
         guard SystemProgram.path(of: "virsh") != nil else { return [] }
         var serving: Set<String> = []
-        for address in guests.addresses { serving.formUnion(await LinkRoute(to: address)?.links ?? []) }
+        for name in guests.addresses + services {
+            let isLink: Bool = FileName.exists("/sys/class/net/\(name)")
+            let route: LinkRoute? = isLink ? LinkRoute(name) : await LinkRoute(to: String(name.prefix { $0 != "/" }))
+            serving.formUnion(route?.links ?? [])
+        }
         var found: [Check] = []
         for (uri, node) in guests.targets.sorted(by: <) {
             guard let check: Check = await diagnosis(of: uri, on: node, serving: serving) else { continue }
@@ -35,7 +41,7 @@ struct MigrationLinkCheck {
         return found
     }
 
-    /// - Parameter serving: the links of the cluster's addresses.
+    /// - Parameter serving: the links of the cluster's addresses and of `services`.
     private func diagnosis(of uri: String, on node: String, serving: Set<String>) async -> Check? {
         guard let host: String = URL(string: uri)?.host(), let usual: LinkRoute = await LinkRoute(to: host) else {
             return nil
@@ -89,7 +95,11 @@ private struct LinkRoute {
                 .first,
             let device = route.firstMatch(of: #/ dev (\S+)/#)?.1
         else { return nil }
-        name = String(device)
+        self.init(String(device))
+    }
+
+    init(_ name: String) {
+        self.name = name
         links = Self.stack(from: name, toward: "lower_")
     }
 
