@@ -115,6 +115,7 @@ def dead_uplink(build: Path, acts: bool) -> float:
             hypervisor.set_uplink(source, "down")
             arrival = machine.wait_on(target)
             machine.check_uninterrupted(source, target)
+            resources.command("cibadmin", "--delete", "--xml-text", '<rsc_location id="needs-link"/>')
             # The client's own connection waits for its next retransmission.
             return float(arrival - drill.t0) / 1e9
 
